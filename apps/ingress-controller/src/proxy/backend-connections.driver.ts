@@ -1,36 +1,14 @@
 import http from 'node:http';
 import http2 from 'node:http2';
 import type { Socket } from 'node:net';
-import type { Readable, Writable } from 'node:stream';
+import type { Writable } from 'node:stream';
 import type { Milliseconds, Timers } from '@orrery/runtime';
 import { goClientOptions, goHttp2Options, withAllHeaders } from '@orrery/runtime/http';
 import type { Endpoint } from '../references/endpoint-pools.ts';
 import { type Headers, withLengthLast, withRepeated } from '../routing/headers.ts';
 import { BackendSocket } from './backend-socket.driver.ts';
-
-/** One request to one endpoint. */
-export interface Call {
-  readonly method: string;
-  readonly target: string;
-  readonly headers: Headers;
-  /** Not read before there is a connection, so that another endpoint can still have it. */
-  readonly body: Readable | undefined;
-  /** For a client that waits for `100 Continue`: called when the endpoint wants the body. */
-  readonly onContinue: (() => void) | undefined;
-  onAnswer(answer: Answer): void;
-  onUpgrade(headers: Headers, socket: Socket): void;
-  /** May come at any time and more than once. Without `isSent`, the endpoint has seen nothing of the request. */
-  onFailure(error: Error, isSent: boolean): void;
-}
-
-export interface Answer {
-  readonly status: number;
-  readonly headers: Headers;
-  /** Left out where HTTP/2's headers have ended the answer, as gRPC's errors do. */
-  readonly body?: Readable;
-  /** After the end of the body; `undefined` where the answer was cut off. */
-  trailers(): Headers | undefined;
-}
+import type { Call } from './call.ts';
+import { isRead, ReadClient } from './read-client.driver.ts';
 
 /** Of all headers of a request or a response, as HTTP/2 has it by default. Cookies and tokens outgrow Node's 16 KiB. */
 export const headerBytesMax = 64 * 1024;
@@ -44,19 +22,31 @@ const continueTime: Milliseconds = 1_000;
 /** Connections to endpoints, kept for further requests. Calls answer a function that gives them up. */
 export class BackendConnections {
   private readonly agent: http.Agent;
+  private readonly reads: ReadClient | undefined;
   private readonly sessions = new Map<string, http2.ClientHttp2Session>();
   private readonly sockets = new Set<Socket>();
 
-  /** An `idleTime` of 0 keeps them until `close`. */
+  /** An `idleTime` of 0 keeps them until `close`, and sends all methods over the same ones. */
   constructor(
     private readonly timers: Timers,
     private readonly idleTime = sharedIdleTime,
   ) {
     this.agent = new http.Agent({ keepAlive: true, timeout: idleTime });
     this.agent.createConnection = ({ host, port }) => this.connect({ host, port } as Endpoint);
+    if (idleTime === 0) return;
+    this.reads = new ReadClient({
+      idleTime,
+      headerBytesMax,
+      connect: (endpoint) => this.connect(endpoint),
+      sendLeniently: (endpoint, call) => this.withNode(endpoint, call),
+    });
   }
 
-  http1({ host, port }: Endpoint, call: Call): () => void {
+  http1(endpoint: Endpoint, call: Call): () => void {
+    return this.reads && isRead(call) ? this.reads.send(endpoint, call) : this.withNode(endpoint, call);
+  }
+
+  private withNode({ host, port }: Endpoint, call: Call): () => void {
     const { method, target: path, body } = call;
     const isChunked = body !== undefined && call.headers['content-length'] === undefined;
     const headers = isChunked ? { ...call.headers, 'transfer-encoding': 'chunked' } : call.headers;
@@ -84,12 +74,8 @@ export class BackendConnections {
       const received = withRepeated(answer.headers, answer.rawHeaders);
       // RFC 9112, section 6.3: the coding wins, and a proxy removes the length.
       if (received['transfer-encoding'] !== undefined) delete received['content-length'];
-      call.onAnswer({
-        status: answer.statusCode ?? 502,
-        headers: received,
-        body: answer,
-        trailers: () => withRepeated(answer.trailers, answer.rawTrailers),
-      });
+      call.onAnswer({ status: answer.statusCode ?? 502, headers: received, body: answer });
+      answer.on('data', call.onData).on('end', () => call.onEnd(withRepeated(answer.trailers, answer.rawTrailers)));
     });
     request.on('upgrade', (answer, socket, rest) => {
       socket.unshift(rest);
@@ -125,12 +111,8 @@ export class BackendConnections {
     stream.on('response', (received, flags, raw?: string[]) => {
       isAnswered = true;
       const body = flags & http2.constants.NGHTTP2_FLAG_END_STREAM ? undefined : stream;
-      call.onAnswer({
-        status: received[':status'] ?? 502,
-        headers: withRepeated(received, raw),
-        body,
-        trailers: () => (stream.rstCode ? undefined : trailers),
-      });
+      call.onAnswer({ status: received[':status'] ?? 502, headers: withRepeated(received, raw), body });
+      body?.on('data', call.onData).on('end', () => call.onEnd(stream.rstCode ? undefined : trailers));
       stream.resume();
     });
     return () => {
@@ -139,6 +121,7 @@ export class BackendConnections {
   }
 
   close(): void {
+    this.reads?.close();
     for (const socket of this.sockets) socket.destroy();
   }
 

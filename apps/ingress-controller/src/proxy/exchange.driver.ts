@@ -1,12 +1,12 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { constants, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
-import type { Socket } from 'node:net';
 import { type Duplex, pipeline, type Readable } from 'node:stream';
 import type { Host, Milliseconds, Timer } from '@orrery/runtime';
 import type { Endpoint, Pool } from '../references/endpoint-pools.ts';
 import { answerHeaders, type Onward, type OwnAnswer } from '../routing/decide.ts';
 import { endToEnd, type Headers, withLengthLast } from '../routing/headers.ts';
-import type { Answer, BackendConnections, Call } from './backend-connections.driver.ts';
+import type { BackendConnections } from './backend-connections.driver.ts';
+import type { Answer, Call } from './call.ts';
 import type { Outliers } from './outliers.ts';
 
 export type Request = IncomingMessage | Http2ServerRequest;
@@ -34,6 +34,9 @@ export class Exchange {
   private call: Call | undefined;
   private giveUp: (() => void) | undefined;
   private attempts = 0;
+  /** Of the response's body, which is paused while the client is behind. */
+  private flow: Answer['body'];
+  private isPaused = false;
   /** Runs while an attempt has no response. */
   private doubt: { readonly timer: Timer; readonly endpoint: Endpoint } | undefined;
 
@@ -83,6 +86,8 @@ export class Exchange {
       body: this.body,
       onContinue: waits ? () => response.headersSent || response.writeContinue() : undefined,
       onAnswer: (received) => this.guarded(() => this.pass(received)),
+      onData: (chunk) => this.call === call && this.passData(chunk),
+      onEnd: (trailers) => this.call === call && this.guarded(() => this.finish(trailers)),
       onUpgrade: (received, socket) => this.tunnel(received, socket, upgrade ? upgrading : undefined),
       onFailure: (error, isSent) => {
         if (this.call !== call) return;
@@ -126,7 +131,7 @@ export class Exchange {
     this.doubt = undefined;
   }
 
-  private pass({ status, headers: received, body, trailers }: Answer): void {
+  private pass({ status, headers: received, body }: Answer): void {
     this.endDoubt('responded');
     const { response } = this.client;
     const headers = answerHeaders(received, this.onward);
@@ -139,20 +144,28 @@ export class Exchange {
     if (!body) out.end();
     // The first part of a stream of events may be long in coming. `flushHeaders` would encode the head as UTF-8.
     else if (headers['content-length'] === undefined && !('stream' in response)) out.write('', 'latin1');
-    body?.on('data', (chunk) => out.write(chunk) || body.pause());
-    out.on('drain', () => body?.resume());
-    body?.on('end', () => this.guarded(() => this.finish(trailers())));
+    this.flow = body;
+  }
+
+  private passData(chunk: Buffer): void {
+    const out = this.client.response as ServerResponse;
+    if (out.write(chunk) || this.isPaused) return;
+    this.isPaused = true;
+    this.flow?.pause();
+    out.once('drain', () => {
+      this.isPaused = false;
+      this.flow?.resume();
+    });
   }
 
   private finish(trailers: Headers | undefined): void {
-    if (!this.call) return;
     if (!trailers) throw new Error('the answer was cut off');
     this.call = undefined;
     this.client.response.addTrailers(endToEnd(trailers));
     this.client.response.end();
   }
 
-  private tunnel(received: Headers, endpoint: Socket, client: Duplex | undefined): void {
+  private tunnel(received: Headers, endpoint: Duplex, client: Duplex | undefined): void {
     this.endDoubt('responded');
     if (!client) {
       endpoint.destroy();

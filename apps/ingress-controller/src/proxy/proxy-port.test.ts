@@ -213,6 +213,24 @@ it.each(['stream', 'connection'])('does not pass an upload as whole whose %s was
   await expect(text(request)).rejects.toThrow('aborted');
 });
 
+it.each(['GET', 'POST'])('reads the response to a %s no faster than its client does', async (method) => {
+  const part = Buffer.alloc(1 << 20, 'x');
+  const stalled = Promise.withResolvers<number>();
+  const port = await serving(async (_, response) => {
+    for (let sent = 0; sent < 64; sent++) {
+      const late = setTimeout(() => stalled.resolve(sent), 200);
+      await new Promise((done) => response.write(part, done));
+      clearTimeout(late);
+    }
+    response.end();
+    stalled.resolve(64);
+  });
+  const { boundPort } = await proxyTo([port]);
+  const [response] = await once(http.request({ host: loopback, port: boundPort, method }).end(), 'response');
+  expect(await stalled.promise).toBeLessThan(64);
+  expect((await buffer(response)).length).toBe(64 * part.length);
+});
+
 it('keeps its connection to an endpoint for the next request', async () => {
   const proxy = await proxyTo([await serving(({ socket }, response) => response.end(String(socket.remotePort)))]);
   expect(await overHttp1(proxy)).toBe(await overHttp2(proxy));
@@ -462,6 +480,19 @@ describe('what Node’s parser refuses', () => {
   it('passes as a response whose lines end with LF alone', async () => {
     const { got } = await through('GET / HTTP/1.1\r\n', 'HTTP/1.0 200 OK\nContent-Type: text/plain\n\nok\n');
     expect(got).toMatch(/^HTTP\/1.1 200 OK\r\ncontent-type: text\/plain\r\n.*\r\nok\n/s);
+  });
+
+  it.each([
+    ['a padded length', 'HTTP/1.1 200 OK\r\ncontent-length: 3  \r\n'],
+    ['a folded line', 'HTTP/1.1 200 OK\r\nodd: a\r\n b\r\ncontent-length: 3\r\n'],
+    ['an unasked 100 before it', 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ncontent-length: 3\r\n'],
+    ['early hints before it', 'HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\ncontent-length: 3\r\n'],
+  ])('passes as a response with %s, and at most the first request is repeated', async (_, head) => {
+    const { port, seen } = await scripted(`${head}connection: close\r\n\r\nok\n`);
+    const proxy = await proxyTo([port]);
+    const results = [await overHttp1(proxy), await overHttp2(proxy), await overHttp1(proxy)];
+    expect(results).toEqual(Array(3).fill('200 ok\n'));
+    expect(seen().match(/^GET/gm)?.length).toBeLessThanOrEqual(4);
   });
 
   it('passes as the method BAN, also later on a connection, with TLS, and with lines that end with LF alone', async () => {
