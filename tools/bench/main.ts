@@ -27,6 +27,7 @@ import { hosts } from './hosts.bench.ts';
 import { idleMemory } from './idle-memory.bench.ts';
 import { ingress } from './ingress.bench.ts';
 import { kwokBenchmarks } from './kwok.bench.ts';
+import { largeState } from './large-state.bench.ts';
 import { logCollector } from './log-collector.bench.ts';
 import { nodeFull, nodeLatency, nodeSimulated } from './node.bench.ts';
 import { observabilityCost } from './observability.bench.ts';
@@ -46,6 +47,7 @@ import { separateServices } from './separate.bench.ts';
 import { serviceBenchmarks } from './services.bench.ts';
 import { slo } from './slo.bench.ts';
 import { storageSpeed } from './storage.bench.ts';
+import { streams } from './streams.bench.ts';
 import { takeover } from './takeover.bench.ts';
 import { testCluster } from './test-cluster.bench.ts';
 import { throughput } from './throughput.bench.ts';
@@ -65,6 +67,8 @@ const benchmarks: readonly Benchmark[] = [
   separateServices,
   slo,
   ...kwokBenchmarks,
+  largeState,
+  streams,
   operatorBenchmark,
   workloads,
   crowdedMemory,
@@ -109,7 +113,7 @@ const against = values.against && resolve(values.against);
 const pairs = Number(values.pairs);
 if (!Number.isInteger(pairs) || pairs < 1) refuse(`--pairs must be a positive integer, not ${values.pairs}`);
 if (against && !existsSync(join(against, 'apps/orrery/dist'))) refuse(`${against} is not a built checkout`);
-const comparable = ['cpu', 'kwok', processModes.name, separateServices.name, slo.name];
+const comparable = ['cpu', 'kwok', processModes.name, separateServices.name, slo.name, largeState.name, streams.name];
 if (against && names.some((name) => !comparable.some((start) => name.startsWith(start))))
   refuse(`only these benchmarks take --against: ${comparable.join(', ')}`);
 if (against && names.length === 0) names.push('cpu');

@@ -17,16 +17,18 @@ export interface Measure<Result> {
 export interface Comparison<Result> {
   readonly name: string;
   readonly measures: readonly Measure<Result>[];
+  /** The binaries that it needs beside upstream's control plane. Default: kwok. */
+  readonly needs?: readonly string[];
   /** On a new cluster of a built checkout, or without one on upstream's control plane. */
   run(folder: string, build: string | undefined): Promise<Result>;
 }
 
 /** Runs this checkout, upstream and the checkout of `--against` in alternating rounds. The figures are medians. */
 export async function besideUpstream<Result>(
-  { name, measures, run }: Comparison<Result>,
+  { name, measures, run, needs }: Comparison<Result>,
   { folder, against, pairs, progress }: Bench,
 ): Promise<Figure[]> {
-  const missing = missingPrograms();
+  const missing = missingPrograms(needs);
   if (missing.length > 0) return [{ name, value: undefined, unit: '', note: `not on PATH: ${missing.join(', ')}` }];
   const side = (title: string, build?: string) => ({ title, build, results: [] as Result[] });
   const [ours, upstream] = [side('Orrery', checkout), side('upstream')];

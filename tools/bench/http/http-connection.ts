@@ -10,6 +10,8 @@ export interface Endpoint {
   readonly host?: string;
   readonly port: number;
   readonly access?: ClusterAccess;
+  /** TLS with any certificate, and none of its own. */
+  readonly isUnverifiedTls?: boolean;
 }
 
 /**
@@ -33,14 +35,22 @@ export class HttpConnection {
     socket.on('close', () => this.fail?.(new Error('the server closed the connection')));
   }
 
-  static async open({ host = '127.0.0.1', port, access }: Endpoint): Promise<HttpConnection> {
-    if (!access) {
+  static async open({ host = '127.0.0.1', port, access, isUnverifiedTls }: Endpoint): Promise<HttpConnection> {
+    if (!access && !isUnverifiedTls) {
       const socket = connectTcp({ port, host });
       await once(socket, 'connect');
       return new HttpConnection(socket);
     }
-    const { certificateAuthority: ca, clientCertificate: cert, clientKey: key } = access;
-    const socket = connectTls({ port, host, ca, cert, key, ALPNProtocols: ['http/1.1'] });
+    const { certificateAuthority: ca, clientCertificate: cert, clientKey: key } = access ?? {};
+    const socket = connectTls({
+      port,
+      host,
+      ca,
+      cert,
+      key,
+      ALPNProtocols: ['http/1.1'],
+      rejectUnauthorized: !isUnverifiedTls,
+    });
     await once(socket, 'secureConnect');
     return new HttpConnection(socket);
   }

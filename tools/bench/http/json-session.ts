@@ -13,6 +13,8 @@ export class JsonSession implements Disposable {
 
   constructor({ server, certificateAuthority: ca, clientCertificate: cert, clientKey: key }: ClusterAccess) {
     this.session = connect(server, { ca, cert, key, settings: { initialWindowSize: streamWindowBytes } });
+    // Its streams get the error too.
+    this.session.on('error', () => undefined);
     this.session.once('connect', () => this.session.setLocalWindowSize(sessionWindowBytes));
   }
 

@@ -1,12 +1,12 @@
-import { spawnSync } from 'node:child_process';
+import { onPath } from '../../setup/on-path.mjs';
 import { addKwokNodes, kwokFlags } from './kwok.ts';
 import { UpstreamControlPlane } from './upstream-control-plane.ts';
 
-const programs = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kwok'] as const;
+const programs = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
-/** The programs of upstream's control plane that are not on PATH. */
-export function missingPrograms(): string[] {
-  return programs.filter((program) => spawnSync(program, ['--version'], { stdio: 'ignore' }).error !== undefined);
+/** The binaries of upstream's control plane, and of `others`, that are not on PATH. */
+export function missingPrograms(others: readonly string[] = ['kwok']): string[] {
+  return [...programs, ...others].filter((program) => !onPath(program));
 }
 
 /** Upstream's control plane on etcd, and kwok's simulated nodes. Resolves when all nodes are Ready. */

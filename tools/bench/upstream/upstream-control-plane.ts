@@ -34,7 +34,7 @@ export class UpstreamControlPlane implements AsyncDisposable {
     mkdirSync(folder, { recursive: true });
     const [port = 0, etcdPort, etcdPeerPort] = await freePorts(3);
     const plane = new UpstreamControlPlane(await credentials(folder, `https://127.0.0.1:${port}`));
-    const { access, files } = plane;
+    const { files } = plane;
     const etcd = `http://127.0.0.1:${etcdPort}`;
     const etcdPeer = `http://127.0.0.1:${etcdPeerPort}`;
     plane.etcdUrl = etcd;
@@ -65,15 +65,12 @@ export class UpstreamControlPlane implements AsyncDisposable {
       'feature-gates': 'WatchList=false',
       ...apiServerFlags,
     });
-    const api = new HttpApiClient(access, new SystemTimers());
     try {
-      await until(async () => (await api.list(Node, {})).items.length === 0);
+      await plane.untilServing();
       return plane;
     } catch (error) {
       await plane[Symbol.asyncDispose]();
       throw error;
-    } finally {
-      api.close();
     }
   }
 
@@ -102,6 +99,21 @@ export class UpstreamControlPlane implements AsyncDisposable {
     server.child.kill('SIGKILL');
     await server[Symbol.asyncDispose]();
     this.servers[at] = new Server('kube-apiserver', server.child.spawnargs.slice(1)).silence();
+  }
+
+  /** Stops all binaries, and starts them again after `meanwhile`. The controllers wait for the API server, since they would exit without it. */
+  async restart(meanwhile?: () => Promise<void>): Promise<void> {
+    await this[Symbol.asyncDispose]();
+    await meanwhile?.();
+    for (const { child } of this.servers.splice(0)) {
+      this.servers.push(new Server(child.spawnfile, child.spawnargs.slice(1)).silence());
+      if (child.spawnfile === 'kube-apiserver') await this.untilServing();
+    }
+  }
+
+  private async untilServing(): Promise<void> {
+    const api = new HttpApiClient(this.access, new SystemTimers());
+    await until(async () => Boolean(await api.list(Node, {}))).finally(() => api.close());
   }
 
   /** Starts a binary that stops with the control plane. */
@@ -167,9 +179,10 @@ async function credentials(folder: string, server: string) {
 export async function until(condition: () => Promise<boolean>, what = "upstream's control plane"): Promise<void> {
   const end = performance.now() + startLimitMs;
   for (;;) {
-    const holds = await condition().catch(() => false);
-    if (holds) return;
-    if (performance.now() > end) throw new Error(`${what} is not ready after ${startLimitMs / 1000} s`);
+    const [result] = await Promise.allSettled([condition()]);
+    if (result.status === 'fulfilled' && result.value) return;
+    const cause = result.status === 'rejected' ? result.reason : undefined;
+    if (performance.now() > end) throw new Error(`${what} is not ready after ${startLimitMs / 1000} s`, { cause });
     await sleep(100);
   }
 }

@@ -23,11 +23,20 @@ export interface UpstreamHost {
  * Upstream's control plane, kubelet on containerd, kube-proxy and CoreDNS, with the archives in `folder/images` imported.
  * Changes the mounts, network and cgroups of the calling process, which must have namespaces of its own. Its processes end with them.
  */
-export async function startUpstreamHost(folder: string, apiServerFlags: Flags = {}): Promise<UpstreamHost> {
+export async function startUpstreamHost(
+  folder: string,
+  apiServerFlags: Flags = {},
+  kubeletSettings: object = {},
+): Promise<UpstreamHost> {
   await runProgram('sh', ['-ec', `${nodeMounts}\n${network}`]);
   const plane = await UpstreamControlPlane.start(folder, apiServerFlags);
   await plane.startControllers({ 'leader-elect': 'false', 'flex-volume-plugin-dir': join(folder, 'plugins') });
-  await writeNodeFiles(folder, { cgroupsPerQOS: true, clusterDNS: [nodeIp], clusterDomain: 'cluster.local' });
+  await writeNodeFiles(folder, {
+    cgroupsPerQOS: true,
+    clusterDNS: [nodeIp],
+    clusterDomain: 'cluster.local',
+    ...kubeletSettings,
+  });
   const start = (command: string) => new Server('sh', ['-c', `cd "$0"; exec ${command} 2>>node.log`, folder]).silence();
   const runtime = start(nodeCommands['container-runtime']);
   await runProgram('sh', ['-ec', nodeCommands.importImages], { cwd: folder });
