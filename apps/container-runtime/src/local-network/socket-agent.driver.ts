@@ -34,7 +34,7 @@ export class SocketAgent {
 
   /** Without `idleMax` the process stays until `stop`. */
   constructor(
-    private readonly namespaces: Namespaces,
+    private readonly namespaces: Pick<Namespaces, 'enter'>,
     private readonly idleMax?: Milliseconds,
   ) {}
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { CriError } from '@orrery/cri';
 import { exitCodeOf, type Processes, type StreamedProcess, type StreamingProcesses } from '@orrery/runtime';
-import type { ExecCommand, PortIo, ProcessIo } from '../cri-service/runtime-driver.ts';
+import type { ExecCommand, ProcessIo } from '../cri-service/runtime-driver.ts';
 import { exists } from '../files/exists.driver.ts';
 import { shellQuoted } from '../pod-faults/network-commands.ts';
 import type { Runc } from './container-process.driver.ts';
@@ -67,46 +67,6 @@ export async function execInContainer(
     signal.removeEventListener('abort', kill);
     for (const kind of ['json', 'log', 'pid']) await rm(file(kind), { force: true });
   }
-}
-
-/** Speaks to a port on localhost inside of a network namespace. */
-export async function connectToPort(
-  processes: StreamingProcesses,
-  netnsPath: string,
-  port: number,
-  io: PortIo,
-  signal: AbortSignal,
-): Promise<void> {
-  const inside = netnsPath === '' ? [] : [`--net=${netnsPath}`];
-  const listeners = await processes.run('nsenter', [...inside, 'ss', '-Hltn', `sport = :${port}`]);
-  const address = loopbackAddress(listeners.stdout);
-  const child = await processes.stream('nsenter', [...inside, 'busybox', 'nc', address, String(port)]);
-  const kill = () => child.kill('SIGKILL');
-  signal.addEventListener('abort', kill, { once: true });
-  if (signal.aborted) kill();
-  let problem = '';
-  try {
-    const exitCode = await connect(child, {
-      stdin: io.incoming,
-      stdout: (chunk) => io.outgoing(chunk),
-      stderr: async (chunk) => {
-        problem += Buffer.from(chunk).toString().slice(0, 1000);
-      },
-    });
-    if (exitCode !== 0 && !signal.aborted)
-      throw new CriError(
-        'unknown',
-        `failed to connect to localhost:${port} inside namespace: ${problem.trim().replace(/^nc: /, '')}`,
-      );
-  } finally {
-    signal.removeEventListener('abort', kill);
-  }
-}
-
-/** IPv4, unless the listeners in the output of `ss` take IPv6 only. Chosen beforehand: the input given to a failed `nc` would be lost. */
-function loopbackAddress(listeners: string): string {
-  const takesIpv4 = /\s(\*|0\.0\.0\.0|127\.0\.0\.1|\[::ffff:127\.0\.0\.1\]):\d/.test(listeners);
-  return !takesIpv4 && /\s\[::1?\]:\d/.test(listeners) ? '::1' : '127.0.0.1';
 }
 
 async function connect(child: StreamedProcess, io: ProcessIo): Promise<number> {

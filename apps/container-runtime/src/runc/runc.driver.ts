@@ -43,11 +43,12 @@ import { interfacesOf, removeEmptyCgroups } from './cgroups.driver.ts';
 import { writeCheckpoint } from './checkpoint.driver.ts';
 import { type BundleOrder, ContainerBundle, type Launch } from './container-bundle.driver.ts';
 import { ContainerProcess, type Runc } from './container-process.driver.ts';
-import { connectToPort, execInContainer } from './exec-process.driver.ts';
+import { execInContainer } from './exec-process.driver.ts';
 import { findLockedFlags } from './locked-flags.driver.ts';
 import { findMachineLimits, type MachineLimits } from './machine-limits.driver.ts';
 import { withNodeOptions } from './node-options.driver.ts';
 import { ociResources } from './oci-spec.ts';
+import { PodPorts } from './pod-ports.driver.ts';
 import { findHandlers, findProgram } from './runtime-handlers.driver.ts';
 import { SandboxNamespaces } from './sandbox-namespaces.driver.ts';
 import { Turnstile } from './turnstile.ts';
@@ -80,6 +81,7 @@ class RuncDriver implements RuntimeDriver {
   private readonly runc: Runc;
   private readonly cni: Cni;
   private readonly namespaces: SandboxNamespaces;
+  private readonly ports = new PodPorts();
   private readonly running = new Map<string, ContainerProcess>();
   private readonly starts: Turnstile;
   private readonly meters = new WeakMap<ContainerRecord, UsageMeter>();
@@ -134,6 +136,7 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async stop(): Promise<void> {
+    await this.ports.stop();
     await this.cni.stop();
     for (const container of this.running.values()) container.close();
   }
@@ -170,6 +173,7 @@ class RuncDriver implements RuntimeDriver {
   }
 
   async stopSandbox(sandbox: SandboxRecord): Promise<void> {
+    await this.ports.release(sandbox.id);
     if (sharesProcesses(sandbox)) await this.stopPause(sandbox);
     const { network } = this.namespaces.pathsOf(sandbox);
     if (network !== undefined) await this.cni.detach(sandbox, (await this.namespaces.isAlive(sandbox)) ? network : '');
@@ -320,8 +324,8 @@ class RuncDriver implements RuntimeDriver {
   }
 
   portForward(sandbox: SandboxRecord, port: number, io: PortIo, signal: AbortSignal): Promise<void> {
-    const { network = '' } = { ...this.config.nodeNamespaces, ...this.namespaces.pathsOf(sandbox) };
-    return connectToPort(this.processes, network, port, io, signal);
+    const { network } = { ...this.config.nodeNamespaces, ...this.namespaces.pathsOf(sandbox) };
+    return this.ports.forward(sandbox.id, network, port, io, signal);
   }
 
   private async createBundle(

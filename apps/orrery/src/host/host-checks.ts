@@ -37,7 +37,6 @@ const usualPrograms = [
   ['flock', 'each node unpacks its own copy of an image'],
   ['fallocate', "containers' raw output stays on disk"],
   ['kill', 'exec commands outlive their timeout'],
-  ['ss', 'port-forward misses servers that listen only on IPv6'],
   ['tc', 'pods cannot get network delay faults'],
   ['perl', 'pods cannot have hostUsers: false'],
 ] as const;

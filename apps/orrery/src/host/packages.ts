@@ -50,7 +50,6 @@ const packages = {
   flock: { linux: 'util-linux', apk: 'flock' },
   fallocate: { linux: 'util-linux', apk: 'util-linux-misc' },
   kill: { linux: 'util-linux', 'apt-get': 'procps', apk: 'busybox' },
-  ss: { linux: 'iproute2', dnf: 'iproute', apk: 'iproute2-ss' },
   tc: { linux: 'iproute2', dnf: 'iproute-tc', apk: 'iproute2-tc' },
   perl: { linux: 'perl', 'apt-get': 'perl-base', dnf: 'perl-interpreter', zypper: 'perl-base' },
   // Debian's is too old, and Ubuntu has none.

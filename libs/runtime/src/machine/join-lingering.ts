@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Milliseconds } from '../time/clock.ts';
 
@@ -21,6 +22,8 @@ export function joinLingering(client: Duplex, server: Duplex, limit = lingerMax)
   };
   client.on('error', () => client.destroy()).once('close', leave);
   server.on('error', () => server.destroy()).once('close', linger);
+  // Nagle's algorithm would hold a small frame back until the peer's delayed acknowledgement.
+  for (const one of [client, server]) if (one instanceof Socket) one.setNoDelay();
   client.pipe(server).pipe(client);
   if (client.destroyed) leave();
 }
