@@ -73,6 +73,18 @@ describe('responses to a client that accepts protobuf', () => {
     expect(watch.bytes).toEqual(Buffer.from(encodeWatchFrame('ADDED', object)));
   });
 
+  it('give the metadata client the same long list as in JSON', async () => {
+    const secrets = '/api/v1/namespaces/default/secrets';
+    const names = Array.from({ length: 201 }, (_, index) => `s${1000 + index}`);
+    await Promise.all(names.map((name) => cluster.cluster.raw.post(secrets, { metadata: { name } })));
+    const accept = metadataAs('PartialObjectMetadataList');
+    const lists = [
+      await decoded(secrets, accept),
+      JSON.parse(String((await send(secrets, accept.split(',')[1])).bytes)),
+    ];
+    for (const list of lists) expect(list.items.map(({ metadata }) => metadata.name)).toEqual(names);
+  });
+
   it('are one WebSocket message for each event of a watch', async () => {
     const { admin, authority } = cluster.certificates;
     const socket = new WebSocket(

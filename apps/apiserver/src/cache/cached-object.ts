@@ -50,6 +50,11 @@ export class CachedObject {
     return object;
   }
 
+  /** Not to be changed. Unlike `object` it keeps nothing: the target of a `WeakRef` lives until the current task ends. */
+  get transient(): ApiObject {
+    return this.shared ?? this.parsed?.deref() ?? decodeObject(this.bytes);
+  }
+
   /** Prepares it for being kept: frees the bytes if they can be made again, or else the message that they came in. */
   trim(): void {
     const { json } = this;

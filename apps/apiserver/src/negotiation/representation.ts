@@ -205,20 +205,11 @@ class Rendered implements Representation {
   }
 
   list(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
-    const items = objects.map((object) => this.converted(object));
     const { info, form } = this.options;
     if (form.as === 'PartialObjectMetadata') throw wrongShape(this.options);
+    if (form.as === 'PartialObjectMetadataList') return this.metadataList(objects, metadata);
+    const items = objects.map((object) => this.converted(object));
     if (form.as === 'Table') return this.respond(this.table(items, metadata), 200);
-    if (form.as !== 'Object') {
-      const apiVersion = `meta.k8s.io/${form.metaVersion}`;
-      const list = {
-        kind: 'PartialObjectMetadataList',
-        apiVersion,
-        metadata,
-        items: items.map((i) => partial(i, form)),
-      };
-      return this.respond(list, 200);
-    }
     const listed = saysKind(info) ? items : items.map(withoutKind);
     return this.respond(
       { kind: info.listKind, apiVersion: apiVersionOf(info), metadata: listMetadataOf(info, metadata), items: listed },
@@ -229,6 +220,15 @@ class Rendered implements Representation {
   watchEvent(type: WatchEventType, object: CachedObject): Uint8Array {
     const shaped = type === 'BOOKMARK' ? this.bookmark(object) : this.changed(object);
     return watchLine(type, encoder.encode(JSON.stringify(shaped)));
+  }
+
+  /** Holds one whole object at a time, and prints the list in pieces: a cluster's largest would not fit into one string. */
+  private metadataList(objects: readonly CachedObject[], metadata: ListMetadata): ApiResponse {
+    const { info, stored, form, pretty } = this.options;
+    const head = { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${form.metaVersion}`, metadata };
+    const items = objects.map((object) => partial(convertVersion(object.transient, stored, info), form));
+    if (pretty || form.encoding === 'yaml') return this.respond({ ...head, items }, 200);
+    return { status: 200, contentType: 'application/json', body: [...printedList(head, items)], negotiated: {} };
   }
 
   /** Of the tables in a watch only the first has columns. */
@@ -292,6 +292,15 @@ class Rendered implements Representation {
     const body: ResponseBody = encoder.encode(`${text}\n`);
     return { status, contentType: 'application/json', body, negotiated: {} };
   }
+}
+
+const itemsPerPiece = 200;
+
+function* printedList(head: object, items: readonly object[]): Generator<Uint8Array> {
+  yield encoder.encode(JSON.stringify({ ...head, items: [] }).slice(0, -2));
+  for (let at = 0; at < items.length; at += itemsPerPiece)
+    yield encoder.encode((at === 0 ? '' : ',') + JSON.stringify(items.slice(at, at + itemsPerPiece)).slice(1, -1));
+  yield listEnd;
 }
 
 /** Upstream's lists of custom resources are unstructured, and so keep an empty token. */

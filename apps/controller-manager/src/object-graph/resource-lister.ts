@@ -6,7 +6,7 @@ import {
   resourceType,
   typedRelease,
 } from '@orrery/api/objects';
-import { type ApiClient, portableType, withSharedResults } from '@orrery/client';
+import { type ApiClient, portableType } from '@orrery/client';
 import { backoffDelay, forEachBounded, type Host, type Milliseconds, type Timer } from '@orrery/runtime';
 import { type GraphResource, resourceKey } from './graph-resources.ts';
 import { ResourceReader } from './resource-reader.ts';
@@ -139,7 +139,8 @@ export class ResourceLister extends ResourceReader {
     const stored = resourceType<ApiObject>(group, version, resource);
     try {
       // That release prefers the storage versions, so trying others would only cost requests.
-      return await withSharedResults(this.api).list(this.release === typedRelease ? stored : portableType(stored));
+      const type = this.release === typedRelease ? stored : portableType(stored);
+      return await this.api.list(type, { metadataOnly: true });
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
