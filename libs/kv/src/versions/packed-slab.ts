@@ -1,8 +1,8 @@
-import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 
 /** A read decompresses whole blocks. */
 export const blockBytes = 32 * 1024;
-const params = { [constants.BROTLI_PARAM_QUALITY]: 1 };
+const params = { [constants.ZSTD_c_compressionLevel]: 1 };
 
 /** Larger than any result, so that zlib allocates one buffer, and than what Node takes from its buffer pool. */
 const chunkSize = blockBytes + 1024;
@@ -19,7 +19,7 @@ export class UnpackedBlocks {
     const [oldest] = this.blocks.size < unpackedBlocksMax ? [] : this.blocks;
     if (oldest) this.blocks.delete(oldest[0]);
     const block = oldest?.[1] ?? Buffer.allocUnsafeSlow(blockBytes);
-    const result = brotliDecompressSync(packed, { chunkSize });
+    const result = zstdDecompressSync(packed, { chunkSize });
     block.set(result);
     free(result);
     this.blocks.set(packed, block);
@@ -41,7 +41,8 @@ export class PackedSlab {
   /** Compresses the next block of `bytes`. False once all are done. */
   packNext(bytes: Uint8Array): boolean {
     const from = this.blocks.length * blockBytes;
-    const result = brotliCompressSync(bytes.subarray(from, from + blockBytes), { params, chunkSize });
+    const block = bytes.subarray(from, from + blockBytes);
+    const result = zstdCompressSync(block, { params, chunkSize, pledgedSrcSize: block.length });
     this.blocks.push(new Uint8Array(result));
     free(result);
     return from + blockBytes < bytes.length;
