@@ -35,6 +35,26 @@ export function decodeFrame(bytes: Uint8Array): Frame | undefined {
   return { kind: frame.readUInt8(8), payload: frame.subarray(frameHeaderBytes, end) };
 }
 
+/** One read of `readFrames`, unless a frame is larger. Other work gets its turn between two reads. */
+const readBytes = 1024 * 1024;
+
+/** The frames of a source of `size` bytes, a batch for each read, up to the first that is incomplete or damaged. */
+export async function* readFrames(source: ByteSource, size: number): AsyncGenerator<Frame[]> {
+  for (let offset = 0, length = readBytes; ;) {
+    let bytes = bytesOf(await source.read(offset, Math.min(length, size - offset)));
+    const frames: Frame[] = [];
+    for (let frame = decodeFrame(bytes); frame; frame = decodeFrame(bytes)) {
+      frames.push(frame);
+      offset += frameHeaderBytes + frame.payload.length;
+      bytes = bytes.subarray(frameHeaderBytes + frame.payload.length);
+    }
+    yield frames;
+    const needed = frameHeaderBytes + (bytes.length < frameHeaderBytes ? 0 : bytes.readUInt32LE(0));
+    if (needed <= bytes.length || offset + needed > size || (frames.length === 0 && needed <= length)) return;
+    length = Math.max(readBytes, needed);
+  }
+}
+
 /** The payload of a frame of a known kind and size; `undefined` where something else is there. */
 export async function readPayload(
   source: ByteSource,

@@ -3,7 +3,7 @@ import { type DiskFile, invariant } from '@orrery/runtime';
 import { changesObject, type Event, isDeletion, keyOf } from '../events.ts';
 import type { Moment } from '../history.ts';
 import { blockBytes, decodeBlock, encodeBlock } from './blocks.ts';
-import { decodeFrame, encodeFrame, FrameKind, frameHeaderBytes, numbersOf } from './frames.ts';
+import { encodeFrame, FrameKind, frameHeaderBytes, numbersOf, readFrames } from './frames.ts';
 import { encodeSummary, type Segment, type SegmentSummary } from './segment.ts';
 import { type BlockEntry, encodeIndex, notReplaced, tagOf } from './segment-index.ts';
 import { SegmentReader } from './segment-reader.ts';
@@ -75,18 +75,18 @@ export class SegmentWriter implements Segment {
   /** Reads a file up to its first bad frame or its seal; the next write cuts that off. `undefined` without a complete checkpoint. */
   static async recover(name: string, file: SegmentFile): Promise<SegmentWriter | undefined> {
     const writer = new SegmentWriter(name, file, 0);
-    const bytes = await file.read(0, file.size);
     let hasCheckpoint = false;
-    for (let frame = decodeFrame(bytes); frame; frame = decodeFrame(bytes.subarray(writer.dataBytes))) {
-      const frameBytes = frameHeaderBytes + frame.payload.length;
-      if (frame.kind === FrameKind.checkpoint) {
-        const [revision = 0, timeMs = 0] = numbersOf(frame.payload);
-        writer.dataBytes += frameBytes;
-        writer.endCheckpoint({ revision, timeMs });
-        hasCheckpoint = true;
-      } else if (frame.kind === FrameKind.block) {
-        writer.recoverBlock(frame.payload, frameBytes);
-      } else break;
+    for await (const frames of readFrames(file, file.size)) {
+      for (const { kind, payload } of frames) {
+        const frameBytes = frameHeaderBytes + payload.length;
+        if (kind === FrameKind.checkpoint) {
+          const [revision = 0, timeMs = 0] = numbersOf(payload);
+          writer.dataBytes += frameBytes;
+          writer.endCheckpoint({ revision, timeMs });
+          hasCheckpoint = true;
+        } else if (kind === FrameKind.block) writer.recoverBlock(payload, frameBytes);
+        else return hasCheckpoint ? writer : undefined;
+      }
     }
     return hasCheckpoint ? writer : undefined;
   }
