@@ -68,3 +68,10 @@ it.each([
     remove: slices,
   });
 });
+
+it('puts the first pod into the empty slice, with one write', () => {
+  const slices = after([], noPods);
+  const { create, update, remove } = planEndpointSlices(service, endpoints(0, 1), slices);
+  expect([create, remove]).toEqual([[], []]);
+  expect(update).toMatchObject([{ metadata: { name: slices[0]?.metadata.name }, ports: [{ port: 80 }] }]);
+});

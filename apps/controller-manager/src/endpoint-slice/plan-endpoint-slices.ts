@@ -86,10 +86,16 @@ function settle(
   const update = kept
     .map((slice) => updated(service, slice, contents.get(slice) ?? [], slice === placeholder))
     .filter((slice, index) => !semanticEqual(slice, kept[index]));
+  const unused = current.filter((slice) => !kept.includes(slice));
+  // As upstream, one update takes the place of a creation and a deletion.
+  const reused = unused.slice(0, create.length).map((slice, index) => {
+    const { endpoints = [], ports = [] } = create[index] as Pick<EndpointSlice, 'endpoints' | 'ports'>;
+    return { ...updated(service, slice, endpoints, false), ports };
+  });
   return {
-    create: isEmpty && placeholder === undefined ? [newSlice(service, family, [], [])] : create,
-    update,
-    remove: current.filter((slice) => !kept.includes(slice)),
+    create: isEmpty && placeholder === undefined ? [newSlice(service, family, [], [])] : create.slice(reused.length),
+    update: [...update, ...reused],
+    remove: unused.slice(reused.length),
   };
 }
 
