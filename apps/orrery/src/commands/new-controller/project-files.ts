@@ -72,7 +72,8 @@ COPY --from=build /operator/package.json ./
 COPY --from=build /operator/node_modules node_modules
 COPY --from=build /operator/dist dist
 USER 1000
-CMD ["node", "dist/main.js"]
+# V8 would otherwise size its heap for the host, and keep garbage of several times the caches.
+CMD ["node", "--max-semi-space-size=4", "--heap-growing-percent=30", "dist/main.js"]
 `;
 
 function readme({ kind, operator, image }: ProjectNames): string {
