@@ -9,7 +9,7 @@ export { LeaseClock } from './leases/lease-clock.ts';
 export type { Lease, LeaseId } from './leases/lease-table.ts';
 export { costOf, QUOTA_BYTES_DEFAULT, Quota } from './quota.ts';
 export { encodeRecords, fieldHead, recordFieldsBytes } from './range/encode-records.ts';
-export { foundRange, recordsOf } from './range/found-range.ts';
+export { recordsOf } from './range/found-range.ts';
 export { type Frame, FrameReader, FrameWriter, SnapshotFormatError } from './snapshot/frames.ts';
 export { type ImportHead, StoreImport } from './snapshot/store-import.ts';
 export { STORE_FRAME_KINDS_END, type StoreRestoration, type StoreSnapshot } from './snapshot/store-snapshot.ts';

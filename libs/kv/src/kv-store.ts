@@ -16,7 +16,7 @@ import { type Lease, type LeaseId, LeaseTable } from './leases/lease-table.ts';
 import { StoreRestoration, StoreSnapshot } from './snapshot/store-snapshot.ts';
 import { FIRST_REVISION, rangeOf, readableRevision, type StoreState } from './store-state.ts';
 import { checkTxn, mayChange } from './txn/txn-check.ts';
-import { FrozenVersions, type KeptVersion } from './versions/frozen-versions.ts';
+import { type FrozenVersion, FrozenVersions } from './versions/frozen-versions.ts';
 import { VersionStore } from './versions/version-store.ts';
 
 export interface KvOptions {
@@ -34,7 +34,7 @@ export interface FrozenStore {
   /** Run to its end, with pauses, before versions are asked for. */
   prepare(): Iterable<undefined>;
   /** In order of revision; as often as wanted, always the same although the store goes on. */
-  versions(): Iterable<KeptVersion>;
+  versions(): Iterable<FrozenVersion>;
   /** Lets go of it. May be called twice. */
   release(): void;
 }
@@ -92,9 +92,9 @@ export class KvStore {
     return result;
   }
 
-  /** Throws `CompactedError`, `FutureRevisionError` and `InvalidCommandError`. */
-  range(request: storagev1.RangeRequest): storagev1.RangeResponse {
-    return rangeOf(this.#state, request);
+  /** Throws `CompactedError`, `FutureRevisionError` and `InvalidCommandError`. A response above `bytesMax` is cut, and says `more`. */
+  range(request: storagev1.RangeRequest, bytesMax?: number): storagev1.RangeResponse {
+    return rangeOf(this.#state, request, bytesMax);
   }
 
   /** A transaction that only reads. Throws what `range` throws, and `InvalidCommandError` where it could change something. */

@@ -21,10 +21,14 @@ export interface StoreState {
 }
 
 /** Throws `CompactedError`, `FutureRevisionError` and `InvalidCommandError`. */
-export function rangeOf(state: StoreState, request: storagev1.RangeRequest): storagev1.RangeResponse {
+export function rangeOf(
+  state: StoreState,
+  request: storagev1.RangeRequest,
+  bytesMax?: number,
+): storagev1.RangeResponse {
   checkRange(request);
   const revision = readableRevision(state, request.revision);
-  return readRange(state.versions, request, revision, revision === state.revision);
+  return readRange(state.versions, request, revision, revision === state.revision, bytesMax);
 }
 
 /** The revision that a reader means; 0 stands for the newest. Throws `CompactedError` and `FutureRevisionError`. */

@@ -29,9 +29,10 @@ export function backupBuckets(content: FrozenStore): BoltBucketContent[] {
 }
 
 function* versionEntries(content: FrozenStore, note: (revision: number) => void): Generator<BoltEntry> {
-  for (const { revision, sub, deleted, record } of content.versions()) {
+  for (const version of content.versions()) {
+    const { revision, sub, deleted, recordBytes } = version;
     note(revision);
-    yield { key: revisionKey(revision, sub, deleted), valueBytes: record.length, value: () => record };
+    yield { key: revisionKey(revision, sub, deleted), valueBytes: recordBytes, value: () => version.record };
   }
 }
 

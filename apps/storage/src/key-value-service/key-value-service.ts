@@ -26,6 +26,8 @@ export interface ServedRequest {
 }
 
 const CONCURRENCY_MAX = 8_192;
+/** Of keys and values in one response. */
+const rangeBytesMax = 4 * 1024 * 1024;
 
 /** Answers key-value requests on the bus: any member's on the subject that all share, this member's on its own. */
 export class KeyValueService {
@@ -68,7 +70,7 @@ export class KeyValueService {
             kind: 'server',
             attributes: { 'orrery.storage.forwarded': !mayForward },
           }));
-    const response = yield* this.parts.executor.executing(request, { mayForward, encoded: data });
+    const response = yield* this.parts.executor.executing(request, { mayForward, encoded: data, rangeBytesMax });
     span?.end(response.result?.$case === 'error' ? storagev1.Error_Code[response.result.value.code] : undefined);
     const reply = encodeResponse(response);
     const seconds = (clock.monotonic() - startedAt) / 1000;

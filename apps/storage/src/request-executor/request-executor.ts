@@ -56,6 +56,8 @@ export interface ExecuteOptions {
   readonly mayForward: boolean;
   /** The request as it came, where it did not come as an object. */
   readonly encoded?: Uint8Array;
+  /** A longer range is cut, and says `more`. */
+  readonly rangeBytesMax?: number;
 }
 
 /**
@@ -98,7 +100,7 @@ export class RequestExecutor {
     if (operation === undefined) {
       return this.#response(errorResult(storagev1.Error_Code.CODE_INVALID_ARGUMENT, 'the request has no operation'));
     }
-    const read = this.#asRead(operation);
+    const read = this.#asRead(operation, options.rangeBytesMax);
     if (read !== undefined) return yield* awaited(this.#read(read));
     if (this.parts.node.isLeader) {
       // The short way of most requests: nobody to look for, nothing to repeat.
@@ -123,14 +125,17 @@ export class RequestExecutor {
   // Reads.
 
   /** How to answer it here; `undefined` where it takes the leader. */
-  #asRead(operation: Operation): Read | undefined {
+  #asRead(operation: Operation, rangeBytesMax?: number): Read | undefined {
     const { state, timers } = this.parts;
     switch (operation.$case) {
       case 'status':
         return { barrier: false, answer: () => ({ $case: 'status', value: memberStatus(this.parts) }) };
       case 'range': {
         const { value } = operation;
-        return { barrier: !value.serializable, answer: () => ({ $case: 'range', value: state.store.range(value) }) };
+        return {
+          barrier: !value.serializable,
+          answer: () => ({ $case: 'range', value: state.store.range(value, rangeBytesMax) }),
+        };
       }
       case 'txn':
         if (mayChange(operation.value)) return undefined;

@@ -5,12 +5,16 @@ import { foundRange } from './found-range.ts';
 
 const { RangeRequest_SortOrder: Order, RangeRequest_SortTarget: Target } = storagev1;
 
-/** Answers a range at `revision`, as etcd does (`applierV3backend.Range`): filters and order first, then the limit; `count` ignores all three. */
+/**
+ * Answers a range at `revision`, as etcd does (`applierV3backend.Range`): filters and order first, then the limit; `count` ignores all three.
+ * A response is cut, and says `more`, before the record that takes it above `bytesMax`, unless that is its first.
+ */
 export function readRange(
   versions: VersionStore,
   request: storagev1.RangeRequest,
   revision: number,
   isNewest: boolean,
+  bytesMax = Number.POSITIVE_INFINITY,
 ): storagev1.RangeResponse {
   const range = keyRange(request.key, request.rangeEnd);
   if (request.countOnly) {
@@ -20,7 +24,13 @@ export function readRange(
   const { rows, count } = plain
     ? firstRows(versions, range, revision, isNewest, request.limit)
     : chosenRows(versions, range, revision, isNewest, request);
-  const limited = request.limit > 0 && rows.length > request.limit ? rows.slice(0, request.limit) : rows;
+  let bytes = 0;
+  // Before any record is read: an old one has to be decompressed.
+  const cut = rows.findIndex((row, at) => {
+    bytes += request.keysOnly ? versions.key(row).length : versions.recordBytes(row);
+    return at > 0 && (at === request.limit || bytes > bytesMax);
+  });
+  const limited = cut < 0 ? rows : rows.slice(0, cut);
   const more = limited.length < (plain ? count : rows.length);
   const facts = { more, count, revision };
   if (request.keysOnly) return { kvs: limited.map((row) => versions.keyValue(row, false)), ...facts };

@@ -11,6 +11,11 @@ export interface KeptVersion {
   readonly record: Uint8Array;
 }
 
+/** Its record is read, and perhaps decompressed, at each access. */
+export interface FrozenVersion extends KeptVersion {
+  readonly recordBytes: number;
+}
+
 /** Keys looked at, or rows moved, between two pauses. */
 const SLICE = 1_024;
 
@@ -44,14 +49,17 @@ export class FrozenVersions {
   }
 
   /** As often as wanted, always the same. */
-  *versions(): Generator<KeptVersion> {
+  *versions(): Generator<FrozenVersion> {
     const { store } = this;
     for (const row of this.#rows) {
       yield {
         revision: store.modRevision(row),
         sub: store.sub(row),
         deleted: store.isDeletion(row),
-        record: store.record(row),
+        recordBytes: store.recordBytes(row),
+        get record() {
+          return store.record(row);
+        },
       };
     }
   }

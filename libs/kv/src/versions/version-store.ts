@@ -127,6 +127,10 @@ export class VersionStore implements RecordMoves {
     return this.#view(row, 0, this.#table.length[row] as number);
   }
 
+  recordBytes(row: number): number {
+    return this.#table.length[row] as number;
+  }
+
   keyValue(row: number, withValue = true): storagev1.KeyValue {
     const table = this.#table;
     const keyLength = this.key(row).length;

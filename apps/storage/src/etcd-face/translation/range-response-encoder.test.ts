@@ -8,10 +8,13 @@ import { rangeResponseEncoder } from './range-response-encoder.ts';
 
 const header = { clusterId: '18446744073709551615', memberId: '7', revision: 301, raftTerm: 3 };
 
-function rangeOf(keys: number, valueBytes: number, limit = 0): storagev1.RangeResponse {
+function rangeOf(keys: number, valueBytes: number, limit = 0, bytesMax?: number): storagev1.RangeResponse {
   const store = new KvStore();
   for (let n = 0; n < keys; n++) store.apply(putCommand(`/key/${n}`, Buffer.alloc(valueBytes + n, 'v')), { time: 0 });
-  return store.range(storagev1.RangeRequest.fromPartial({ key: Buffer.from('/'), rangeEnd: Buffer.from([0]), limit }));
+  return store.range(
+    storagev1.RangeRequest.fromPartial({ key: Buffer.from('/'), rangeEnd: Buffer.from([0]), limit }),
+    bytesMax,
+  );
 }
 
 describe.each([
@@ -35,7 +38,7 @@ describe.each([
 
 describe('a range that is too long for one message on the bus', () => {
   it.each([20, 5])('is cut, of %d keys', (keys) => {
-    const value = rangeOf(keys, 1_000_000);
+    const value = rangeOf(keys, 1_000_000, 0, 4 * 1024 * 1024);
     const encoded = encodeResponse({ header: undefined, result: { $case: 'range', value } });
     const { result } = storagev1.Response.decode(encoded);
     expect(result).toMatchObject({ $case: 'range', value: { more: true, count: keys, kvs: { length: 4 } } });
