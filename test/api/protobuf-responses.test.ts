@@ -1,6 +1,12 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { decodeProtobuf, encodeWatchFrame, protobufMediaType as protobuf, protobufWatchMediaType } from '@orrery/api';
+import {
+  type ApiObject,
+  decodeProtobuf,
+  encodeWatchFrame,
+  protobufMediaType as protobuf,
+  protobufWatchMediaType,
+} from '@orrery/api';
 import { WebSocket } from 'ws';
 import { HttpsCluster } from '../support/https-cluster.ts';
 import { type ExchangeOptions, exchange } from '../support/https-exchange.ts';
@@ -80,9 +86,9 @@ describe('responses to a client that accepts protobuf', () => {
     const accept = metadataAs('PartialObjectMetadataList');
     const lists = [
       await decoded(secrets, accept),
-      JSON.parse(String((await send(secrets, accept.split(',')[1])).bytes)),
+      JSON.parse(String((await send(secrets, accept.slice(accept.indexOf(',') + 1))).bytes)),
     ];
-    for (const list of lists) expect(list.items.map(({ metadata }) => metadata.name)).toEqual(names);
+    for (const list of lists) expect(list.items.map(({ metadata }: ApiObject) => metadata.name)).toEqual(names);
   });
 
   it('are one WebSocket message for each event of a watch', async () => {

@@ -14,7 +14,7 @@ import { type RegistryEvent, readRegistryEvent } from '@orrery/client';
 import { registryv1 } from '@orrery/proto';
 import { REGISTRY_PREFIX } from '@orrery/registry-log';
 import { Backoff, errorMessage, forEachOf, type Host, runTask, sleepOrStop, type Timer } from '@orrery/runtime';
-import type { KeyValueStore, StoredValue } from '../storage/key-value-store.ts';
+import type { KeyValueStore } from '../storage/key-value-store.ts';
 import { RevisionCompactedError, StorageUnavailableError, ValueTooLargeError } from '../storage/storage-errors.ts';
 import { CachedObject } from './cached-object.ts';
 import { ResourceCache, untrimmedMax } from './resource-cache.ts';
@@ -197,8 +197,8 @@ export class ObjectCache {
     this.failure = failure;
   }
 
-  private async readAll(): Promise<{ revision: number; items: StoredValue[] }> {
-    const items: StoredValue[] = [];
+  private async readAll(): Promise<{ revision: number; items: CachedObject[] }> {
+    const items: CachedObject[] = [];
     let revision: number | undefined;
     let from = REGISTRY_PREFIX;
     let limit = pageMax;
@@ -206,7 +206,9 @@ export class ObjectCache {
       try {
         const page = await this.store.page({ prefix: REGISTRY_PREFIX, from, limit, revision });
         revision ??= page.revision;
-        items.push(...page.items);
+        // At once, so that the page's buffer can be freed.
+        for (const { key, value, modRevision } of page.items)
+          items.push(new CachedObject(key, modRevision, spliceResourceVersion(value, modRevision)));
         const last = page.items[page.items.length - 1];
         if (!page.more || last === undefined) return { revision, items };
         from = `${last.key}\0`;
@@ -217,14 +219,11 @@ export class ObjectCache {
     }
   }
 
-  private replaceAll(revision: number, items: readonly StoredValue[]): void {
+  private replaceAll(revision: number, items: readonly CachedObject[]): void {
     this.fillCount += 1;
     this.startRevision = revision;
     for (const { part } of this.parts()) part.reset(revision);
-    for (const item of items) {
-      const bytes = spliceResourceVersion(item.value, item.modRevision);
-      this.partOf(item.key).load(new CachedObject(item.key, item.modRevision, bytes));
-    }
+    for (const item of items) this.partOf(item.key).load(item);
     this.filledOnce = true;
     this.failure = undefined;
     this.missedRevision = 0;

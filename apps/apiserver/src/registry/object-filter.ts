@@ -27,7 +27,8 @@ export class ObjectFilter {
 
   matches(cached: CachedObject): boolean {
     if (!cached.key.startsWith(this.prefix)) return false;
-    if (this.name && cached.object.metadata.name !== this.name) return false;
+    // By the key, which spares parsing all other objects.
+    if (this.name && !cached.key.endsWith(this.name)) return false;
     if (this.nodeName && (cached.object as Pod).spec.nodeName !== this.nodeName) return false;
     if (!this.labels.empty && !this.labels.matches(cached.object.metadata.labels)) return false;
     if (this.shard && !this.shard.matches(cached.object)) return false;

@@ -128,10 +128,17 @@ function continuedState({ revision }: ContinueToken): ReadState {
 
 /** The first `limit` objects that match; 0: all of them. As upstream, a full page is continued even if nothing after it matches. */
 function pageOf(objects: readonly CachedObject[], filter: ObjectFilter, limit: number): ObjectPage {
-  const matching = filter.everything ? objects : objects.filter((object) => filter.matches(object));
+  const matching = filter.everything ? objects : firstMatching(objects, filter, limit);
   if (limit <= 0 || matching.length < limit || matching[limit - 1] === objects.at(-1))
     return { objects: matching, more: false };
   return { objects: matching.slice(0, limit), more: true, remaining: matching.length - limit };
+}
+
+/** Looks no further than the page's end, or reading all pages would take quadratic time. */
+function firstMatching(objects: readonly CachedObject[], filter: ObjectFilter, limit: number): CachedObject[] {
+  const matching: CachedObject[] = [];
+  for (const object of objects) if (filter.matches(object) && matching.push(object) === limit) break;
+  return matching;
 }
 
 function metadataOf({ objects, more, remaining }: ObjectPage, filter: ObjectFilter, revision: number): ListMetadata {
