@@ -10,9 +10,6 @@ const scale = Number(process.env.ORRERY_BENCH_SCALE ?? 1);
 const objects = Math.ceil(10_000 * scale);
 const unrelatedMegabytes = Math.ceil(300 * scale);
 
-/** As in the scaffold's Dockerfile. */
-const heapFlags = ['--max-semi-space-size=4', '--heap-growing-percent=30'];
-
 const measures: readonly (readonly [keyof OperatorCost, title: string, unit: string])[] = [
   ['seconds', `reconcile ${objects} objects`, 's'],
   ['requests', 'requests', ''],
@@ -66,5 +63,5 @@ async function buildOperators(folder: string): Promise<Record<'ours' | 'theirs',
   copyFileSync(join(sources, 'token-operator.mjs'), script);
   const module = join(checkout, 'test/explore/operators');
   await runProgram('go', ['-C', module, 'build', '-buildvcs=false', '-o', binary, join(sources, 'token_operator.go')]);
-  return { ours: [process.execPath, ...heapFlags, script], theirs: [binary] };
+  return { ours: [process.execPath, script], theirs: [binary] };
 }
